@@ -7,6 +7,7 @@
 #include "broker/api/rights.hpp"
 #include "broker/api/services.hpp"
 #include "broker/metadata/feature_decisions.hpp"
+#include "common/base/endian.hpp"
 
 #include <algorithm>
 
@@ -41,9 +42,7 @@ bool is_meant(const ApiVersionsRequest& request, const Services& services, const
     if (pair == nullptr)
         return request.cluster_id == services.cluster_id && request.node_id == self;
     if (request.cluster_id != pair->cluster_id) return false;
-    // A second address stands in for a broker of another cluster, so it must not refuse. Java 4.4
-    // closes a refused connection only if its metadata lists that node, which is not so for a group
-    // coordinator or during a bootstrap. It then cannot use the node until the connection expires.
+    // A second address stands in for a broker of the other cluster, so it must not refuse.
     return pair->is_second_address || request.node_id == pair->shown(self);
 }
 
@@ -62,6 +61,16 @@ ErrorCode check(
             return ErrorCode::kRebootstrapRequired;
     }
     return ErrorCode::kNone;
+}
+
+// After REBOOTSTRAP_REQUIRED, Java 4.4 closes only the connections of the nodes in its metadata.
+// That leaves out a group coordinator, and any node if the client has just bootstrapped again.
+// Unless the broker closes such a connection, the client cannot use the node until it expires.
+std::optional<Error> reason_to_close(const BufferChain& response) {
+    // Every version begins with the error code.
+    const ErrorCode code{load_be<std::int16_t>(response.joined().data())};
+    if (code != ErrorCode::kRebootstrapRequired) return std::nullopt;
+    return Error(code, "the client expected another cluster or broker at this address");
 }
 
 ApiVersionsResponse::ApiVersion row(
@@ -135,6 +144,7 @@ void add_api_versions(ApiRegistry& registry, Services& services) {
         }
     );
     registry.answer_unsupported(kApiVersionsKey, unsupported_version);
+    registry.close_after(kafka::ApiKey::kApiVersions, reason_to_close);
 }
 
 }  // namespace sealane::broker

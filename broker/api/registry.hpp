@@ -92,6 +92,9 @@ struct ApiEntry {
     std::function<bool()> is_offered;
     // Set for ApiVersions alone: the version-0 body for a version that is not served.
     std::function<BufferChain()> answer_unsupported;
+    // If this returns an error, a client's connection is closed after the response has been sent.
+    // It is not called for `later` replies.
+    std::function<std::optional<Error>(const BufferChain& response)> reason_to_close;
 };
 
 class ApiRegistry {
@@ -171,6 +174,9 @@ class ApiRegistry {
 
     void offer_if(kafka::ApiKey key, std::function<bool()> is_offered) {
         entries_.at(static_cast<std::int16_t>(key)).is_offered = std::move(is_offered);
+    }
+    void close_after(kafka::ApiKey key, decltype(ApiEntry::reason_to_close) reason) {
+        entries_.at(static_cast<std::int16_t>(key)).reason_to_close = std::move(reason);
     }
     // Requests for which `is_local` holds are not forwarded to the active controller.
     void keep_local(kafka::ApiKey key, decltype(ApiEntry::is_local) is_local) {

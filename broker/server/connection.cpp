@@ -209,6 +209,18 @@ void Connection::finish() {
     wake_writer();
 }
 
+void Connection::finish_if_last(const ApiEntry& api, const BufferChain& response) {
+    // A node shares one connection among all the nodes that it expects at an address.
+    if (!api.reason_to_close || says_it_is_node()) return;
+    const std::optional<Error> reason = api.reason_to_close(response);
+    if (!reason) return;
+    log_.info(
+        "connection closed after its response",
+        {{"peer", stream_->peer().address}, {"listener", listener_}, {"error", *reason}}
+    );
+    finish();
+}
+
 void Connection::wake_writer() {
     writer_may_rest_ = false;
     if (!writer_rests_ || closed_) {
@@ -484,7 +496,7 @@ Task<bool> Connection::serve(BufferSlice frame) {
     context.client_id = std::move(header->client_id).value_or("");
     note_client_id(context);
     if (needs_review() && !co_await review_kind()) co_return false;
-    if (!is_introduced_ && !co_await admit_peer(context.client_id)) co_return false;
+    if (!is_introduced_ && !co_await admit_peer()) co_return false;
     co_return co_await run_handler(*api, request, std::move(context), std::move(frame));
 }
 
@@ -525,8 +537,10 @@ Task<bool> Connection::run_handler(
     if (is_away()) co_await go_to_own_shard();
     if (const auto* error = std::get_if<Error>(&form))
         co_return !error->is_stopped() && refuse("connection closed: bad request", *error);
-    if (const auto* response = std::get_if<BufferChain>(&form))
+    if (const auto* response = std::get_if<BufferChain>(&form)) {
         answer(request, request.framed(*response));
+        finish_if_last(api, *response);
+    }
     if (std::holds_alternative<std::monostate>(form)) answer(request, {});
     co_return true;
 }

@@ -123,8 +123,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
     );
     [[nodiscard]] runtime::Task<void> return_overdraft();
     [[nodiscard]] runtime::Task<bool> serve(BufferSlice frame);
-    [[nodiscard]] runtime::Task<bool> admit_peer(std::string client_id);
+    [[nodiscard]] runtime::Task<bool> admit_peer();
     void note_client_id(const RequestContext& context);
+    [[nodiscard]] bool says_it_is_node() const;
     [[nodiscard]] PeerKind proved_kind() const;
     [[nodiscard]] bool needs_review() const { return awaits_review_ || proved_kind() > kind_; }
     // False: the connection was closed.
@@ -143,6 +144,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     // Gives back what only a busy connection needs.
     void become_quiet();
     void drain();
+    void finish_if_last(const ApiEntry& api, const BufferChain& response);
     bool refuse(std::string_view event, const Error& error);
     void fill(ReplyQueue::Place place, BufferChain reply);
     void give_back_everything();

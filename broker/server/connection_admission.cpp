@@ -49,10 +49,13 @@ Task<bool> Connection::review_kind() {
     co_return !closed_;
 }
 
-Task<bool> Connection::admit_peer(std::string client_id) {
+bool Connection::says_it_is_node() const {
+    return claimed_ == PeerKind::kNode && shared_.config.is_node_listener(listener_);
+}
+
+Task<bool> Connection::admit_peer() {
     is_introduced_ = true;
-    const bool names_node = claims_node_ || client_id.starts_with("broker-");
-    of_client_ = !serves_controller_ && !(names_node && shared_.config.is_node_listener(listener_));
+    of_client_ = !serves_controller_ && !says_it_is_node();
     if (!of_client_) co_return true;
     const Instant until = shared_.delays_clients_until;
     while (!closed_ && shared_.world.now() < until) (void)co_await drained_.wait_until(until);

@@ -1,6 +1,6 @@
 sealane_test(broker_app_test
     SOURCES config_file_test.cpp broker_bad_input_test.cpp broker_batches_test.cpp broker_lifecycle_test.cpp
-            broker_produce_test.cpp broker_topics_test.cpp
+            broker_produce_test.cpp broker_topics_test.cpp expected_broker_test.cpp
     DEPS sealane_broker sealane_broker_config_file sealane_runtime_asio sealane_kafka_records
          sealane_telemetry)
 
