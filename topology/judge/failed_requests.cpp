@@ -9,6 +9,14 @@ bool refuses_operator(const Error& error) {
            code == ErrorCode::kClusterAuthorizationFailed;
 }
 
+std::string failed_contact_text(const Error& error) {
+    return refuses_operator(error) ? "refuses the operator" : "does not respond";
+}
+
+std::string restored_contact_text(const Error& error) {
+    return refuses_operator(error) ? "accepts the operator" : "responds";
+}
+
 bool rules_out_check(const Error& error) {
     const ErrorCode code = error.code();
     return code == ErrorCode::kTopicAuthorizationFailed ||

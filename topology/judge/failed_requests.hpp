@@ -7,6 +7,10 @@ namespace sealane::topology {
 
 // Whether a connection has failed although the cluster runs, as with an expired certificate.
 [[nodiscard]] bool refuses_operator(const Error& error);
+// Continues the name of a cluster that the operator has failed to contact with this error.
+[[nodiscard]] std::string failed_contact_text(const Error& error);
+// Continues the same name in "rerun this command when NAME".
+[[nodiscard]] std::string restored_contact_text(const Error& error);
 // Whether the operator lacks an ACL for a check, or the cluster is too old for it.
 [[nodiscard]] bool rules_out_check(const Error& error);
 

@@ -56,6 +56,9 @@ class ClusterPool {
     // The same if the cluster runs and refuses the operator, for example because a certificate has
     // expired. Unlike silence, a refusal shows that the cluster is alive.
     [[nodiscard]] const Error* refusal(const std::string& cluster) const;
+    [[nodiscard]] bool may_be_down(const std::string& cluster) const {
+        return silent(cluster) != nullptr && refusal(cluster) == nullptr;
+    }
     [[nodiscard]] runtime::Task<void> stop();
 
  private:

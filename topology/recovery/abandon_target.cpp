@@ -6,6 +6,7 @@
 #include "common/link/kafka_fence.hpp"
 #include "common/link/link_order.hpp"
 #include "topology/base/response_timeout.hpp"
+#include "topology/judge/failed_requests.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/model/kafka_fencing.hpp"
@@ -43,14 +44,14 @@ Task<Result<std::optional<Fence>>> fence_of(
                                                                : std::optional(Fence{});
 }
 
-// Silent for as long as the link's `detection` says.
+// Silent for as long as the link's `detection` says. A cluster that refuses the operator is alive.
 Task<bool> is_lost(ClusterPool& pool, const Link& moved, Instant deadline) {
     runtime::World& world = pool.world();
     const auto target = pool.get(moved.to.value);
     const Instant began = world.now();
     while (target) {
         const Status answered = co_await (*target)->refresh({}, world.now() + kLookPatience);
-        if (answered) co_return false;
+        if (answered || refuses_operator(answered.error())) co_return false;
         if (world.now() - began >= moved.detection || world.now() + kLookAtTargetAgain >= deadline)
             break;
         co_await world.sleep(kLookAtTargetAgain);
@@ -158,7 +159,7 @@ Task<Result<AbandonPlan>> plan_abandon_target(
     AbandonPlan plan;
     plan.link = link;
     if (fence->topics.empty()) {
-        plan.target_is_lost = pool.silent(link.to.value) != nullptr;
+        plan.target_is_lost = pool.may_be_down(link.to.value);
         // A source that has lifted a fence may have done so in an earlier run of this operation.
         if (plan.target_is_lost && fence->since == kNoLeaderEpoch)
             plan.unheard_epoch = AuthorityEpoch{fence->authority_epoch}.next_of_target().value;

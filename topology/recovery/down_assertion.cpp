@@ -23,13 +23,16 @@ runtime::Task<Result<FailoverOptions>> check_down_assertion(
                               : "")
         );
     co_await pool.call(named, deadline);
-    for (const std::string& name : named)
-        if (pool.silent(name) == nullptr || pool.refusal(name) != nullptr)
-            co_return fail(
-                ErrorCode::kPolicyViolation,
-                name + " responds, although --down names it. Nothing was changed; see: " +
-                    SuggestedCommand{"status"}.text()
-            );
+    for (const std::string& name : named) {
+        if (pool.may_be_down(name)) continue;
+        const Error* const refusal = pool.refusal(name);
+        co_return fail(
+            ErrorCode::kPolicyViolation,
+            name + " responds" + (refusal != nullptr ? " (" + refusal->to_string() + ")" : "") +
+                ", although --down names it. Nothing was changed; see: " +
+                SuggestedCommand{"status"}.text()
+        );
+    }
     FailoverOptions options;
     // The partner of a lost primary may have taken over.
     options.force = link.far_pair.empty() || !link.or_from || names_partner;

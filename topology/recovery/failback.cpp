@@ -1,5 +1,6 @@
 #include "topology/recovery/failback.hpp"
 
+#include "topology/judge/failed_requests.hpp"
 #include "topology/judge/link_findings.hpp"
 #include "topology/judge/next_step.hpp"
 #include "topology/links/current_primary.hpp"
@@ -83,9 +84,10 @@ Task<Result<FailbackStep>> plan_failback(ClusterPool& pool, const Link& link, In
     co_await pool.call({link.from.value, link.to.value}, deadline);
     for (const std::string& cluster : {link.from.value, link.to.value})
         if (const Error* const silent = pool.silent(cluster))
-            co_return fail(
-                silent->in("a failback needs both clusters; rerun it when " + cluster + " responds")
-            );
+            co_return fail(silent->in(
+                "a failback needs both clusters; rerun it when " + cluster + " " +
+                restored_contact_text(*silent)
+            ));
     SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
     const Link* const reverse = reverse_link(pool.topology(), link);
     LinkStatus back;

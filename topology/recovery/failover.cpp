@@ -46,7 +46,7 @@ Task<Source> look_at_source(ClusterPool& pool, const Link& link, Instant deadlin
     if (pool.silent(name) == nullptr) co_await pool.call({name}, deadline);
     const Error* silent = pool.silent(name);
     SourceSigns signs;
-    signs.answers = silent == nullptr || pool.refusal(name) != nullptr;
+    signs.answers = !pool.may_be_down(name);
     Source source;
     source.sign = name + " answers" + (silent == nullptr ? "" : ": " + silent->to_string());
     while (true) {

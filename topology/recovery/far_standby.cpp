@@ -255,7 +255,7 @@ Task<Status> check_far_failover(
     const auto other = from_other_cluster(pool.topology(), link);
     if (!is_far || !other || options.force) co_return Status{};
     if (!link.or_from) co_await pool.call({link.from.value, other->from.value}, deadline);
-    if (pool.silent(link.from.value) == nullptr || pool.silent(other->from.value) != nullptr)
+    if (pool.silent(link.from.value) == nullptr || pool.may_be_down(other->from.value))
         co_return Status{};
     SEALANE_CO_TRY(const Link* const inner, link_within_pair(pool.topology(), link));
     co_return fail(

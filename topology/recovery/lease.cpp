@@ -5,6 +5,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
+#include "topology/judge/failed_requests.hpp"
 #include "topology/links/link_lease.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/model/internal_topics.hpp"
@@ -81,7 +82,9 @@ Task<Status> check_may_continue_alone(ClusterPool& pool, const Link& link, Insta
     const std::string& source = link.from.value;
     co_await pool.call({source}, deadline);
     if (const Error* silent = pool.silent(source))
-        co_return fail(silent->in(source + " cannot continue alone, because it does not respond"));
+        co_return fail(silent->in(
+            source + " cannot continue alone, because it " + failed_contact_text(*silent)
+        ));
     const auto state =
         co_await link_state(pool, link, std::min(deadline, pool.world().now() + kHolderPatience));
     if (state && state->has_taken_over())

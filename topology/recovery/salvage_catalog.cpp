@@ -4,6 +4,7 @@
 #include "common/config/scalar.hpp"
 #include "common/failover/authority_epoch.hpp"
 #include "common/link/many_partitions.hpp"
+#include "topology/judge/failed_requests.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/recovery/far_salvage.hpp"
 #include "topology/recovery/stranded_topics.hpp"
@@ -39,8 +40,9 @@ class CatalogReader {
         if (reads_other) SEALANE_CO_CHECK(co_await add_kept(link.or_from->value));
         if (link.or_from && !reads_other)
             catalog_.notes.push_back(
-                link.or_from->value +
-                " does not answer; it may have more salvage, or have produced some"
+                link.or_from->value + " " +
+                failed_contact_text(*pool_.silent(link.or_from->value)) +
+                "; it may have more salvage, or have produced some"
             );
         if (reports.target) SEALANE_CO_CHECK(co_await add_kept(link.to.value));
         if (!reports.target && (stranded || catalog_.journals.empty()))

@@ -1,6 +1,7 @@
 #include "topology/recovery/site.hpp"
 
 #include "common/runtime/task_group.hpp"
+#include "topology/judge/failed_requests.hpp"
 #include "topology/judge/link_findings.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/written_side.hpp"
@@ -122,12 +123,12 @@ Task<Status> check_left_primary(ClusterPool& pool, const SiteOrder& order, SiteM
         co_return fail(ErrorCode::kInvalidRequest, std::move(why));
     }
     move.state = MoveState::kElsewhere;
-    const bool is_silent = pool.silent(link.from.value) != nullptr;
+    const Error* const silent = pool.silent(link.from.value);
     if (!status.writes_at_target()) {
         // The silent cluster may have taken over without the target's knowledge.
-        if (is_silent)
-            move.reason = link.from.value + " does not answer, so only " + link.to.value +
-                          " has reported which cluster is the primary";
+        if (silent != nullptr)
+            move.reason = link.from.value + " " + failed_contact_text(*silent) + ", so only " +
+                          link.to.value + " has reported which cluster is the primary";
         co_return Status{};
     }
     move.needs_rejoin =
@@ -135,10 +136,10 @@ Task<Status> check_left_primary(ClusterPool& pool, const SiteOrder& order, SiteM
     if (order.kind == SiteOrder::Kind::kFailover) {
         const FenceOutcome fence = co_await fence_source(pool, link, deadline);
         if (!fence.fenced && !status.has(FindingKind::kSourceFollows)) move.reason = fence.text;
-        if (is_silent) add_reason(move, "It is unknown whether it was fenced earlier.");
-    } else if (move.needs_rejoin && is_silent) {
-        move.reason =
-            link.from.value + " does not answer, so it is unknown whether it has rejoined";
+        if (silent != nullptr) add_reason(move, "It is unknown whether it was fenced earlier.");
+    } else if (move.needs_rejoin && silent != nullptr) {
+        move.reason = link.from.value + " " + failed_contact_text(*silent) +
+                      ", so it is unknown whether it has rejoined";
     } else if (move.needs_rejoin) {
         move.switchover = SwitchoverPlan{link, true, status.authority_epoch};
     }
@@ -229,7 +230,7 @@ Task<Status> plan_site_move(ClusterPool& pool, const SiteOrder& order, SiteMove&
     if (const auto& own = &forward == &link ? reports.target : reports.source; !own)
         co_return fail(
             ErrorCode::kInvalidRequest,
-            link.to.value + " does not answer: " + own.error().to_string()
+            link.to.value + " " + failed_contact_text(own.error()) + ": " + own.error().to_string()
         );
     const auto primary = current_primary(pool.topology(), forward, reports);
     if (primary == link.to.value) {

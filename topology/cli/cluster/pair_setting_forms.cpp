@@ -5,6 +5,7 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/judge/failed_requests.hpp"
 #include "topology/links/pair_status.hpp"
 
 namespace sealane::topology {
@@ -40,7 +41,8 @@ Task<Result<std::vector<std::string>>> responding_sites(
         if (const Error* silent = pool.silent(site))
             error = Error(
                 silent->code(),
-                site + " does not respond, so nothing was done: " + silent->detail() +
+                site + " " + failed_contact_text(*silent) +
+                    ", so nothing was done: " + silent->detail() +
                     "; to use only the other cluster, replace --pair by --cluster"
             );
     co_await pool.stop();

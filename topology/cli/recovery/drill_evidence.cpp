@@ -15,6 +15,7 @@
 #include "topology/drill/drill_run.hpp"
 #include "topology/drill/drill_verdict.hpp"
 #include "topology/drill/report.hpp"
+#include "topology/judge/failed_requests.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/who_asks.hpp"
 #include "topology/recovery/far_standby.hpp"
@@ -37,7 +38,8 @@ Task<std::string> failed_abort_advice(ClusterPool& pool, const Link& link) {
     const std::string& standby = link.to.value;
     co_await pool.call({standby}, pool.world().now() + kAbortAdviceTimeout);
     const auto primary = pool.get(link.from.value);
-    if (!primary || pool.silent(standby) == nullptr) co_return "";
+    const Error* const silent = pool.silent(standby);
+    if (!primary || silent == nullptr) co_return "";
     kafka::MirrorLinksRequest request;
     request.link_name = link.name.value;
     const auto known = co_await client::send_link_request(
@@ -46,13 +48,12 @@ Task<std::string> failed_abort_advice(ClusterPool& pool, const Link& link) {
     const auto stops_writes = [&link](const kafka::MirrorLinksResponse::Fence& fence) {
         return fence.link == link.name.value && fence.planned && !fence.topics.empty();
     };
-    if (known && std::ranges::any_of(known->fences, stops_writes))
+    if (pool.may_be_down(standby) && known && std::ranges::any_of(known->fences, stops_writes))
         co_return "if " + standby + " is off, " + link.from.value + " can continue without it: " +
             link_command("switchover", link.name.value, " --abort --force");
-    co_return "only " + standby +
-        " knows whether a drill is open, so rerun this when it responds. To see where clients can "
-        "write: " +
-        SuggestedCommand{"status"}.text();
+    co_return "only " + standby + " knows whether a drill is open, so rerun this when it " +
+        restored_contact_text(*silent) +
+        ". To see where clients can write: " + SuggestedCommand{"status"}.text();
 }
 
 // An abort cannot stop the fault that a live run causes, so the operator ends a local run first.
@@ -132,7 +133,10 @@ Task<Entries> read_journals(CommandContext context, const Topology& topology, In
     Entries all;
     for (const std::string& name : clusters) {
         if (const Error* silent = pool.silent(name)) {
-            note(name + " does not answer, so drills may be missing: " + silent->to_string());
+            note(
+                name + " " + failed_contact_text(*silent) +
+                ", so drills may be missing: " + silent->to_string()
+            );
             continue;
         }
         const auto cluster = pool.get(name);

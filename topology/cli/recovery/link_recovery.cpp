@@ -13,6 +13,7 @@
 #include "topology/drill/application_reader.hpp"
 #include "topology/drill/drill_history.hpp"
 #include "topology/drill/group_kinds_check.hpp"
+#include "topology/judge/failed_requests.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
@@ -268,7 +269,7 @@ Task<Result<ExitCode>> abort_switch(const LinkSession& session) {
             " has opened its topics by then: " +
             link_command("switchover", session.name, " --abort --force")
         );
-    if (session.pool.silent(link.to.value) != nullptr && !session.options().force)
+    if (session.pool.may_be_down(link.to.value) && !session.options().force)
         note(
             "If " + link.to.value + " is off, " + link.from.value + " can continue without it: " +
             link_command("switchover", session.name, " --abort --force")
@@ -394,8 +395,11 @@ Task<Result<ExitCode>> rejoin(const LinkSession& session) {
     };
     auto planned = co_await make_plan();
     for (const std::string& cluster : {session.link.from.value, session.link.to.value})
-        if (!planned && session.pool.silent(cluster) != nullptr)
-            note("A rejoin needs both clusters. Rerun this command when " + cluster + " responds.");
+        if (const Error* const silent = session.pool.silent(cluster); silent != nullptr && !planned)
+            note(
+                "A rejoin needs both clusters. Rerun this command when " + cluster + " " +
+                restored_contact_text(*silent) + "."
+            );
     SEALANE_CO_TRY(RejoinPlan plan, std::move(planned));
     const std::string old = plan.link.from.value;
     if (plan.stage == RejoinPlan::Stage::kNotBegun) {
@@ -623,10 +627,7 @@ Status check_rejoin_ends(const ClusterPool& pool, const Link& link) {
         if (const Error* const silent = pool.silent(cluster))
             return fail(
                 silent->code(),
-                cluster +
-                    (pool.refusal(cluster) != nullptr ? " refuses the operator"
-                                                      : " does not respond") +
-                    " (" + silent->detail() +
+                cluster + " " + failed_contact_text(*silent) + " (" + silent->detail() +
                     "), so it is unknown whether a rejoin is needed. When that is fixed, run: " +
                     suggested_rejoin(link).text()
             );

@@ -39,8 +39,8 @@ Result<std::optional<std::size_t>> named_side(const Invocation& invocation, cons
 }
 
 void note_far_alternative(const ClusterPool& pool, const Pair& pair, const PairDirection& now) {
-    const auto is_silent = [&pool](const Text& name) { return pool.silent(name.value) != nullptr; };
-    if (!pair.far || now.far_writes || !std::ranges::all_of(pair.clusters, is_silent)) return;
+    const auto may_be_down = [&pool](const Text& name) { return pool.may_be_down(name.value); };
+    if (!pair.far || now.far_writes || !std::ranges::all_of(pair.clusters, may_be_down)) return;
     note(
         "If both sites stay down, fail over to the far standby: " +
         SuggestedCommand{"pair failover", {pair.name.value, pair.far->cluster.value}}.text()

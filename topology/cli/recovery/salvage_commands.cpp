@@ -10,6 +10,7 @@
 #include "topology/cli/topology_source.hpp"
 #include "topology/cluster/record_json.hpp"
 #include "topology/cluster/start_place.hpp"
+#include "topology/judge/failed_requests.hpp"
 #include "topology/links/site_progress.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/salvage_replay.hpp"
@@ -104,10 +105,10 @@ Task<Result<std::vector<SalvageCatalog>>> far_catalogs(
     if (!pair.far) co_return catalogs;
     const FarStandby& far = *pair.far;
     co_await pool.call({far.cluster.value}, pool.world().now() + patience);
-    if (pool.silent(far.cluster.value) != nullptr) {
+    if (const Error* const silent = pool.silent(far.cluster.value)) {
         note(
-            "warning: " + far.cluster.value +
-            " does not respond, so any salvage of its links is left out"
+            "warning: " + far.cluster.value + " " + failed_contact_text(*silent) +
+            ", so any salvage of its links is left out"
         );
         co_return catalogs;
     }

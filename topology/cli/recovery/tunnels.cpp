@@ -30,8 +30,7 @@ runtime::Task<Status> check_source_behind_nat(
     const Topology& topology = pool.topology();
     const std::string& site = link.from.value;
     const Status readable = co_await check_link_source(pool, link, deadline - pool.world().now());
-    if (readable || pool.silent(site) == nullptr || pool.refusal(site) != nullptr)
-        co_return readable;
+    if (readable || !pool.may_be_down(site)) co_return readable;
     SEALANE_CO_TRY(const auto options, client_options(topology, *topology.find_cluster(site)));
     std::string ssh = "ssh -N";
     int port = kFirstTunnelPort;

@@ -89,8 +89,7 @@ Task<boost::json::array> skip_remote_links(
         if (is_remote_site(pool.topology(), cluster.name.value)) sites.insert(cluster.name.value);
     co_await pool.call(sites, pool.world().now() + timeout);
     const auto is_away = [&](const Text& end) {
-        return sites.contains(end.value) && pool.silent(end.value) != nullptr &&
-               pool.refusal(end.value) == nullptr;
+        return sites.contains(end.value) && pool.may_be_down(end.value);
     };
     std::map<const Link*, std::string> reasons;
     const auto find_reason = [&](std::size_t i) -> Task<Status> {

@@ -1,5 +1,6 @@
 // The new primary is lost before the old one has heard of the failover.
 #include "tests/unit/topology/pair/pair_bench.hpp"
+#include "topology/recovery/down_assertion.hpp"
 #include "topology/recovery/failover_report.hpp"
 
 #include <gmock/gmock.h>
@@ -104,6 +105,34 @@ TEST(Abandon, OfAStandbyThatNeverTookOverLeavesTheNextFailoverIntact) {
         co_await b.write("target", kOrders, {"c"});
         co_await b.rejoin();
         EXPECT_EQ(co_await b.read("source", kOrders), (Texts{"a", "b", "c"}));
+    });
+}
+
+TEST(Abandon, APrimaryThatRefusesTheOperatorIsNotLost) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await replicate_orders(b);
+        co_await b.stop_mirror();
+        co_await b.fail_over();
+        co_await b.replicate();
+        co_await reject_operator(*b.pool, "target");
+        const auto plan = co_await plan_failover(*b.pool, b.link("back"), {}, b.soon());
+        EXPECT_THAT(error_text(plan), HasSubstr("target answers, so no record has to be lost"));
+        const auto down =
+            co_await check_down_assertion(*b.pool, b.link("link"), "target", {"target"}, b.soon());
+        EXPECT_THAT(error_text(down), HasSubstr("target responds (TLS_FAILED"));
+    });
+}
+
+TEST(Abandon, ASwitchoverIsNotAbortedWithoutATargetThatRefusesTheOperator) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await replicate_orders(b);
+        co_await reject_operator(*b.pool, "target");
+        const auto abort = [&b] {
+            return abort_switchover(*b.pool, b.link("link"), {.force = true}, b.soon());
+        };
+        EXPECT_THAT(error_text(co_await abort()), HasSubstr("TLS_FAILED"));
+        co_await b.set_running(b.bench.broker("target"), false);
+        must(co_await abort());
     });
 }
 

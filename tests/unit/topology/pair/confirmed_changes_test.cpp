@@ -51,10 +51,6 @@ Task<void> commit_with_metadata(ThreeSites& sites, std::string group, std::strin
     must(co_await client::commit_offsets(sites.cluster("korea"), group, offsets, {}, sites.soon()));
 }
 
-std::string error_text(const Status& status) {
-    return status ? "" : status.error().to_string();
-}
-
 TEST(ConfirmedChanges, ToTopicsAreAtTheStandbyAtOnce) {
     ThreeSites(3).play([](ThreeSites& sites) -> Task<void> {
         const PairSync before = (co_await sites.status()).sync;

@@ -124,6 +124,10 @@ TEST(FarStandby, FencesALostPairWhenItReturnsAndSalvagesItsTail) {
         must(co_await commit_at(sites, "korea", "pair:shop:billing", 2));
         co_await sites.apply("korea", &SiteProcess::crash);
         EXPECT_FALSE(co_await op.fail_over("dr")) << "tokyo is up";
+        const Link* const far = co_await op.open("dr");
+        co_await reject_operator(*sites.pool, "tokyo");
+        const auto plan = co_await plan_failover(*sites.pool, *far, {}, sites.soon());
+        EXPECT_TRUE(error_text(plan).contains("the pair can continue there")) << error_text(plan);
         co_await sites.apply("tokyo", &SiteProcess::crash);
         co_await sites.apply("region-m", &SiteProcess::start);
         must(co_await op.fail_over("dr"));

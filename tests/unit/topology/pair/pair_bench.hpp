@@ -24,6 +24,22 @@ inline void must(const Status& status) {
     EXPECT_TRUE(status) << status.error().to_string();
 }
 
+// From here on, the pool's handshakes with the cluster fail, as with a rejected certificate.
+inline Task<void> reject_operator(ClusterPool& pool, std::string cluster) {
+    client::ClusterClient* const accepted = must(pool.get(cluster));
+    client::ClientOptions options = accepted->options();
+    options.tls = options.tls ? std::nullopt : std::optional(runtime::TlsIdentity{});
+    co_await accepted->stop();
+    pool.open(cluster, std::move(options));
+    co_await pool.call({cluster}, pool.world().now() + 30s);
+    EXPECT_NE(pool.refusal(cluster), nullptr);
+}
+
+template <class T>
+std::string error_text(const Result<T>& result) {
+    return result ? "" : result.error().to_string();
+}
+
 using mirror::testing::copy_disk_tree;
 
 class PairBench {

@@ -2,6 +2,7 @@
 #include "tests/unit/topology/pair/pair_bench.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/recovery/failback.hpp"
+#include "topology/recovery/lease.hpp"
 #include "topology/recovery/site_report.hpp"
 
 #include <gmock/gmock.h>
@@ -150,7 +151,7 @@ TEST(Site, APrimaryIsNotElsewhereJustBecauseNeitherClusterAnswers) {
             co_await b.set_running(b.bench.broker(cluster), false);
         const SitePlan done = co_await leave_site(b, SiteKind::kFailover, "target");
         EXPECT_FALSE(done.is_complete());
-        EXPECT_THAT(done.moves.at(0).reason, ::testing::HasSubstr("source does not answer"));
+        EXPECT_THAT(done.moves.at(0).reason, HasSubstr("source does not respond"));
     });
 }
 
@@ -163,7 +164,7 @@ TEST(Site, APrimaryIsNotElsewhereJustBecauseTheOldOneIsFenced) {
         for (const SiteKind kind : {SiteKind::kSwitchover, SiteKind::kFailover}) {
             const SitePlan done = co_await leave_site(b, kind, "source");
             EXPECT_FALSE(done.is_complete());
-            EXPECT_THAT(done.moves.at(0).reason, HasSubstr("target does not answer"));
+            EXPECT_THAT(done.moves.at(0).reason, HasSubstr("target does not respond"));
         }
     });
 }
@@ -274,10 +275,30 @@ TEST(Site, TheLossOfTheStandbysSiteMovesNothing) {
         co_await b.set_running(b.bench.broker("target"), false);
         SitePlan done = co_await leave_site(b, SiteKind::kFailover, "target");
         EXPECT_EQ(done.moves.at(0).state, SiteState::kElsewhere) << site_outcome_text(done);
-        EXPECT_THAT(site_outcome_text(done), HasSubstr("target does not answer, so only source"));
+        EXPECT_THAT(site_outcome_text(done), HasSubstr("target does not respond, so only source"));
         done = co_await leave_site(b, SiteKind::kSwitchover, "source");
-        EXPECT_THAT(done.moves.at(0).reason, HasSubstr("target does not answer"));
+        EXPECT_THAT(done.moves.at(0).reason, HasSubstr("target does not respond"));
         co_await b.write("source", kOrders, {"b"});
+    });
+}
+
+TEST(Site, AClusterThatRefusesTheOperatorIsNotCalledSilent) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await set_up_sites(b);
+        co_await reject_operator(*b.pool, "target");
+        const auto refusal = HasSubstr("target refuses the operator");
+        for (const std::string site : {"target", "source"}) {
+            const SitePlan done = co_await leave_site(b, SiteKind::kSwitchover, site);
+            EXPECT_THAT(done.moves.at(0).reason, refusal) << site;
+        }
+        const auto step = co_await plan_failback(*b.pool, b.link("link"), b.soon());
+        EXPECT_THAT(error_text(step), HasSubstr("when target accepts the operator"));
+        const Status alone = co_await check_may_continue_alone(*b.pool, b.link("back"), b.soon());
+        EXPECT_THAT(error_text(alone), HasSubstr("it refuses the operator"));
+        EXPECT_FALSE(b.pool->may_be_down("target"));
+        co_await b.set_running(b.bench.broker("target"), false);
+        co_await b.pool->call({"target"}, b.soon());
+        EXPECT_TRUE(b.pool->may_be_down("target"));
     });
 }
 
