@@ -17,6 +17,10 @@ std::string restored_contact_text(const Error& error) {
     return refuses_operator(error) ? "accepts the operator" : "responds";
 }
 
+std::string refusal_remark(const Error* refusal) {
+    return refusal != nullptr ? " (" + refusal->to_string() + ")" : "";
+}
+
 bool rules_out_check(const Error& error) {
     const ErrorCode code = error.code();
     return code == ErrorCode::kTopicAuthorizationFailed ||

@@ -11,6 +11,8 @@ namespace sealane::topology {
 [[nodiscard]] std::string failed_contact_text(const Error& error);
 // Continues the same name in "rerun this command when NAME".
 [[nodiscard]] std::string restored_contact_text(const Error& error);
+// Continues "NAME responds" with the refusal in parentheses. It is empty without a refusal.
+[[nodiscard]] std::string refusal_remark(const Error* refusal);
 // Whether the operator lacks an ACL for a check, or the cluster is too old for it.
 [[nodiscard]] bool rules_out_check(const Error& error);
 

@@ -51,7 +51,11 @@ Task<bool> is_lost(ClusterPool& pool, const Link& moved, Instant deadline) {
     const Instant began = world.now();
     while (target) {
         const Status answered = co_await (*target)->refresh({}, world.now() + kLookPatience);
-        if (answered || refuses_operator(answered.error())) co_return false;
+        if (answered) co_return false;
+        if (refuses_operator(answered.error())) {
+            pool.set_silent(moved.to.value, answered.error());
+            co_return false;
+        }
         if (world.now() - began >= moved.detection || world.now() + kLookAtTargetAgain >= deadline)
             break;
         co_await world.sleep(kLookAtTargetAgain);
@@ -159,7 +163,8 @@ Task<Result<AbandonPlan>> plan_abandon_target(
     AbandonPlan plan;
     plan.link = link;
     if (fence->topics.empty()) {
-        plan.target_is_lost = pool.may_be_down(link.to.value);
+        // The source is not fenced, and a target that refuses cannot be asked about a takeover.
+        plan.target_is_lost = pool.silent(link.to.value) != nullptr;
         // A source that has lifted a fence may have done so in an earlier run of this operation.
         if (plan.target_is_lost && fence->since == kNoLeaderEpoch)
             plan.unheard_epoch = AuthorityEpoch{fence->authority_epoch}.next_of_target().value;
@@ -185,8 +190,8 @@ Task<Result<AbandonPlan>> plan_abandon_target(
     if (!plan.target_is_lost && !options.force)
         co_return fail(
             ErrorCode::kInvalidRequest,
-            link.to.value +
-                " answers, so no record has to be lost. Rejoin, and then switch over: " +
+            link.to.value + " answers" + refusal_remark(pool.refusal(link.to.value)) +
+                ", so no record has to be lost. Rejoin, and then switch over: " +
                 link_command("rejoin", link.name.value) +
                 "\nTo give up what it has got since it took over: " +
                 link_command("failover", name, " --force")

@@ -1,5 +1,7 @@
 #include "topology/recovery/down_assertion.hpp"
 
+#include "topology/judge/failed_requests.hpp"
+
 namespace sealane::topology {
 
 runtime::Task<Result<FailoverOptions>> check_down_assertion(
@@ -23,16 +25,14 @@ runtime::Task<Result<FailoverOptions>> check_down_assertion(
                               : "")
         );
     co_await pool.call(named, deadline);
-    for (const std::string& name : named) {
-        if (pool.may_be_down(name)) continue;
-        const Error* const refusal = pool.refusal(name);
-        co_return fail(
-            ErrorCode::kPolicyViolation,
-            name + " responds" + (refusal != nullptr ? " (" + refusal->to_string() + ")" : "") +
-                ", although --down names it. Nothing was changed; see: " +
-                SuggestedCommand{"status"}.text()
-        );
-    }
+    for (const std::string& name : named)
+        if (!pool.may_be_down(name))
+            co_return fail(
+                ErrorCode::kPolicyViolation,
+                name + " responds" + refusal_remark(pool.refusal(name)) +
+                    ", although --down names it. Nothing was changed; see: " +
+                    SuggestedCommand{"status"}.text()
+            );
     FailoverOptions options;
     // The partner of a lost primary may have taken over.
     options.force = link.far_pair.empty() || !link.or_from || names_partner;

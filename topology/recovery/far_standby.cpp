@@ -5,6 +5,7 @@
 #include "common/kafka/messages/clients.hpp"
 #include "common/runtime/at_once.hpp"
 #include "topology/base/response_timeout.hpp"
+#include "topology/judge/failed_requests.hpp"
 #include "topology/judge/pair_findings.hpp"
 #include "topology/links/far_status.hpp"
 #include "topology/links/mirror_word.hpp"
@@ -260,8 +261,9 @@ Task<Status> check_far_failover(
     SEALANE_CO_TRY(const Link* const inner, link_within_pair(pool.topology(), link));
     co_return fail(
         ErrorCode::kInvalidRequest,
-        inner->to.value + " answers, so the pair can continue there: " +
-            takeover_command("failover", *inner).text() + "\nTo give up the whole pair: " +
+        inner->to.value + " answers" + refusal_remark(pool.refusal(inner->to.value)) +
+            ", so the pair can continue there: " + takeover_command("failover", *inner).text() +
+            "\nTo give up the whole pair: " +
             takeover_command("failover", link).with({{"force"}}).text()
     );
 }

@@ -485,8 +485,8 @@ Task<Result<AbortOutcome>> abort_switchover(
     }
     co_await pool.call({link.to.value}, deadline);
     if (const Error* silent = pool.silent(link.to.value)) {
-        if (!options.force || !pool.may_be_down(link.to.value))
-            co_return fail(silent->in(link.to.value));
+        const bool may_be_off = options.other_side_is_off || pool.may_be_down(link.to.value);
+        if (!options.force || !may_be_off) co_return fail(silent->in(link.to.value));
         SEALANE_CO_CHECK(check_target_is_off(link, options.other_side_is_off));
         SEALANE_CO_CHECK(co_await check_may_continue_alone(pool, link, deadline));
         SEALANE_CO_CHECK(co_await check_has_pairs_data(pool, link, deadline));

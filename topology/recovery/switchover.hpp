@@ -67,8 +67,8 @@ enum class AbortOutcome : std::uint8_t {
 };
 
 // Aborts a switchover whose target has not opened yet. With `force` the source continues although
-// the target does not answer, but not if the target refuses the operator and so still runs. It also
-// fails if the source's fence could not be lifted.
+// the target does not answer. A target that refuses the operator still runs, so that case needs
+// `other_side_is_off` too. It also fails if the source's fence could not be lifted.
 [[nodiscard]] runtime::Task<Result<AbortOutcome>> abort_switchover(
     ClusterPool& pool, const Link& link, FailoverOptions options, Instant deadline
 );

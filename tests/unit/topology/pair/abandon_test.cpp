@@ -116,7 +116,7 @@ TEST(Abandon, APrimaryThatRefusesTheOperatorIsNotLost) {
         co_await b.replicate();
         co_await reject_operator(*b.pool, "target");
         const auto plan = co_await plan_failover(*b.pool, b.link("back"), {}, b.soon());
-        EXPECT_THAT(error_text(plan), HasSubstr("target answers, so no record has to be lost"));
+        EXPECT_THAT(error_text(plan), HasSubstr("target answers (TLS_FAILED"));
         const auto down =
             co_await check_down_assertion(*b.pool, b.link("link"), "target", {"target"}, b.soon());
         EXPECT_THAT(error_text(down), HasSubstr("target responds (TLS_FAILED"));
@@ -127,10 +127,11 @@ TEST(Abandon, ASwitchoverIsNotAbortedWithoutATargetThatRefusesTheOperator) {
     PairBench().run([](PairBench& b) -> Task<void> {
         co_await replicate_orders(b);
         co_await reject_operator(*b.pool, "target");
-        const auto abort = [&b] {
-            return abort_switchover(*b.pool, b.link("link"), {.force = true}, b.soon());
+        const auto abort = [&b](FailoverOptions options = {.force = true}) {
+            return abort_switchover(*b.pool, b.link("link"), options, b.soon());
         };
         EXPECT_THAT(error_text(co_await abort()), HasSubstr("TLS_FAILED"));
+        must(co_await abort({.force = true, .other_side_is_off = true}));
         co_await b.set_running(b.bench.broker("target"), false);
         must(co_await abort());
     });
